@@ -15,9 +15,11 @@
 #include "proto/perm.h"
 
 #define S 1000000000ULL
-#define OFFER_NS S /* between two offers: who has it keeps it as long as they come */
+/* Between two offers: who has it keeps it as long as they come, who was busy begins with the next. */
+#define OFFER_NS (S / 10)
 #define ANSWER_NS (5 * S) /* without a word he is not waited for */
 #define HOPE_NS (10 * S) /* that there will be a majority */
+#define GRACE_NS (10 * S) /* for who is about to have it, above twice the majority's time */
 #define STEPS_PER_PAGE 65536UL /* that a script may take: its length is no limit */
 
 static const char not_ready[] = "store not ready";
@@ -331,7 +333,7 @@ propose(struct raft *raft)
 	end(raft);
 }
 
-/* Who is slower than others twice over gets a snapshot later. */
+/* Who is far slower than others gets a snapshot later, which costs him a restart. */
 static void
 decide(struct raft *raft)
 {
@@ -341,7 +343,8 @@ decide(struct raft *raft)
 
 	if (majority && loading->enough == 0)
 		loading->enough = now;
-	if (majority && (!more || now - loading->enough > loading->enough - loading->begun + S)) {
+	if (majority &&
+	    (!more || now - loading->enough > loading->enough - loading->begun + GRACE_NS)) {
 		propose(raft);
 	} else if (!majority && !more && now - loading->begun > HOPE_NS) {
 		serve_refuse(raft, &loading->origin, REFUSED_BUSY,

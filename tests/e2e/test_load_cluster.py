@@ -5,6 +5,7 @@ import http.client
 import json
 import os
 import random
+import signal
 import threading
 import time
 
@@ -59,6 +60,20 @@ def test_bad_file(cluster, tmp_path, leads):
         assert names(node) == [["old", 3]]
     assert send(asked, "/db/load", body).status == 200
     cluster.wait_equal(NAMES, NEW)
+
+
+def test_a_slow_member_is_waited_for(cluster, tmp_path):
+    """Left behind, it would need a snapshot and a restart, which its own clients would notice."""
+    leader = cluster.leader()
+    slow = next(n for n in cluster.nodes if n is not leader)
+    body, writer = make_file(tmp_path / "f", 3000), slow.workers()["sql"]
+    os.kill(writer, signal.SIGSTOP)
+    pause = threading.Timer(2.5, os.kill, (writer, signal.SIGCONT))
+    pause.start()
+    assert send(leader, "/db/load", body).status == 200
+    pause.join()
+    cluster.wait_equal(NAMES, NEW)
+    assert slow.workers()["sql"] == writer
 
 
 def test_who_was_away(cluster, tmp_path):
