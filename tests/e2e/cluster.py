@@ -21,14 +21,17 @@ class Cluster:
         for _ in range(count):
             self.add()
 
-    def add(self, *flags, **more):
-        """One more member, through the first."""
+    def launch(self, *flags, **more):
+        """One more node, which is to join through the first."""
         node = Node("-node-id", str(len(self.nodes) + 1), *PATIENT, *self.flags, *flags, **more)
         if self.nodes:
             node.flags += ["-join", "127.0.0.1:%d" % self.nodes[0].raft_port]
         self.nodes.append(node)
-        node.start()
-        return node
+        return node.launch()
+
+    def add(self, *flags, **more):
+        """One more member."""
+        return settled(self.launch(*flags, **more).wait_ready())
 
     def add_behind(self, wires, prepare=lambda node: None):
         """One more, whom the others reach by way of these only."""
@@ -39,7 +42,7 @@ class Cluster:
         if self.nodes:
             node.flags += ["-join", "127.0.0.1:%d" % getattr(self.nodes[0], "advertised", self.nodes[0].raft_port)]
         self.nodes.append(node)
-        return node.start()
+        return settled(node.start())
 
     def close(self):
         for node in self.nodes:
@@ -139,6 +142,24 @@ class Clients:
 
 def status(node):
     return node.get("/status").json
+
+
+def settled(node):
+    """A newcomer is ready a moment before it has its vote: what a test does to members must not fall in between."""
+    def raft():
+        with contextlib.suppress(OSError, http.client.HTTPException, KeyError, ValueError):
+            return status(node)["store"]["raft"]
+        return {}
+
+    def votes():
+        seen.update(raft())
+        return seen.get("voter")
+
+    seen = raft()  # nothing, where it takes a password
+    if seen and not any(flag.startswith("-raft-non-voter") for flag in node.flags):
+        wait_for(votes, LIMIT, "a vote")
+        wait_for(lambda: raft().get("commit_index", 0) >= seen["last_log_index"], LIMIT, "the commit of the vote")
+    return node
 
 
 def state(node):
