@@ -56,5 +56,7 @@ noreturn void fatalx(const char *, ...) __attribute__((format(printf, 1, 2)));
  */
 #define LOG_STATUS_SYNC 74 /* EX_IOERR of sysexits.h */
 noreturn void fatal_sync(const char *, ...) __attribute__((format(printf, 1, 2)));
+/* The status of sql when it has installed the leader's database: no failure, the node starts anew. */
+#define LOG_STATUS_INSTALLED 75
 
 #endif

@@ -93,7 +93,8 @@ struct master {
 	bool failed; /* a worker said that the node can not go on */
 	char failure[512];
 	int64_t restarts_ms[RESTARTS_IN_A_MINUTE]; /* when the node was last restarted */
-	uint64_t node_restarts;
+	uint64_t node_restarts; /* after a failure */
+	bool restarted; /* the node was, for whatever reason */
 	/* Of -extensions-path: a line for each, its SHA-256 and name. */
 	char extensions[EXTENSIONS_MAX * (EXTENSION_NAME_MAX + 66) + 1];
 	struct watched watched[WATCHED_MAX];

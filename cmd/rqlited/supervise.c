@@ -4,7 +4,8 @@
  * http and read are expendable: one that dies is started again alone, and its
  * peers get a fresh socket.  When any other worker dies, the rest is stopped and
  * the whole node starts again, the listeners staying open.  Five times in a
- * minute, and the master gives up with the reason.
+ * minute, and the master gives up with the reason.  It starts again in the same way,
+ * but with no failure counted, when sql has installed the leader's database.
  *
  * Stopping goes in the order in which work flows: http drains first, while raft sees to it that
  * the cluster goes on without this node; then read, sql, and last those who only answer questions.
@@ -158,13 +159,11 @@ clear_board(const struct master *master)
 }
 
 static void
-restart_node(struct master *master, const char *reason)
+restart_node(struct master *master)
 {
-	log_as("rqlited", "restarting the node: %s", reason);
 	reap_all(master);
-	count_restart(master, reason);
 	clear_board(master);
-	master->node_restarts++;
+	master->restarted = true;
 	master->opened = false;
 	reload_worker_died(master, false);
 	start_workers(master);
@@ -185,14 +184,15 @@ describe_death(const struct worker *worker, int status, char *text, size_t size)
 static void
 worker_died(struct master *master, struct worker *worker, int status)
 {
+	bool installed = worker->role == ROLE_SQL && WIFEXITED(status) &&
+			 WEXITSTATUS(status) == LOG_STATUS_INSTALLED;
 	char reason[256];
 
 	describe_death(worker, status, reason, sizeof(reason));
 	chan_fini(&worker->chan);
 	worker->state = WORKER_DEAD;
-	worker->restarts++;
 	if (master->stopping) {
-		if (!WIFEXITED(status) || WEXITSTATUS(status) != 0)
+		if (!installed && (!WIFEXITED(status) || WEXITSTATUS(status) != 0))
 			log_as("rqlited", "%s while stopping", reason);
 		return;
 	}
@@ -207,8 +207,16 @@ worker_died(struct master *master, struct worker *worker, int status)
 		log_error_as("rqlited", "%s: a flush to disk failed, not starting again", reason);
 		give_up(master);
 	}
+	if (installed) {
+		restart_node(master);
+		return;
+	}
+	worker->restarts++;
 	if (!role_facts(worker->role)->alone) {
-		restart_node(master, reason);
+		log_as("rqlited", "restarting the node: %s", reason);
+		count_restart(master, reason);
+		master->node_restarts++;
+		restart_node(master);
 		return;
 	}
 	log_as("rqlited", "%s, starting it again", reason);

@@ -162,7 +162,7 @@ wire_http(struct master *master, struct worker *worker)
 	tell(worker, "http-cert", flags->http_cert);
 	tell(worker, "http-key", flags->http_key);
 	tell(worker, "http-ca-cert", flags->http_ca_cert);
-	tell_bool(worker, "again", worker->restarts + master->node_restarts > 0);
+	tell_bool(worker, "again", worker->restarts > 0 || master->restarted);
 	tell_bool(worker, "node-tls", flags->node_cert[0] != '\0');
 	tell_bool(worker, "http-verify-client", flags->http_verify_client);
 	tell(worker, "http-verify-common-name", flags->http_verify_common_name);

@@ -1,6 +1,7 @@
 """A node whose log can't be filled from the leader's gets the database first."""
 
 import os
+import re
 import signal
 import threading
 import time
@@ -67,6 +68,15 @@ def test_who_joins_late_gets_the_database(cluster):
         late.start()
     assert restores(late) == (0, 1)
     assert late.query("SELECT max(id) FROM t", "linearizable") == first.query("SELECT max(id) FROM t")
+
+
+def test_to_start_anew_with_it_is_no_failure(cluster):
+    """Alerts go by these counters, and five failures in a minute end a node."""
+    late = cluster.add()
+    assert restores(late) == (1, 0)
+    restarts = re.findall(r"^rqlited_(?:node|worker)_restarts_total\S* (\d+)", late.get("/metrics").text, re.M)
+    assert set(restarts) == {"0"}
+    assert "exited with status" not in late.log
 
 
 def test_all_of_a_larger_one_comes(cluster):

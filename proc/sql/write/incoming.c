@@ -8,6 +8,7 @@
 #include <inttypes.h>
 #include <sqlite3.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -201,9 +202,10 @@ incoming_on_end(void *state, struct chan *chan, const union msg *msg, int fd)
 	apply_free(sql->apply);
 	store_close(sql->store);
 	if (store_install(&config, &at, &error) == -1)
-		log_warnx("%s", error.text);
-	else
-		counter_add(sql->counters, COUNTER_RESTORES, 1);
-	fatalx("the leader's database is installed as of entry %" PRIu64 ": starting anew with it",
+		fatalx("the leader's database can't be installed: %s", error.text);
+	counter_add(sql->counters, COUNTER_RESTORES, 1);
+	log_as("sql",
+	    "the leader's database is installed as of entry %" PRIu64 ": starting anew with it",
 	    end->index);
+	exit(LOG_STATUS_INSTALLED);
 }
