@@ -164,6 +164,10 @@ send_entries(struct core *core, struct peer *peer)
 		CORE_MARK(pipeline_full);
 		return (false);
 	}
+	/* Clients wait while the disk is read; each answer brings a tick, so the pipeline fills. */
+	if (peer->next < core->first && peer->inflight_count > 0 &&
+	    core->log_reads++ >= LOG_READS_MAX)
+		return (false);
 	if ((count = collect(core, peer->next, &bytes)) == 0)
 		return (false);
 	m = new_append(core, peer, peer->next - 1);

@@ -160,6 +160,7 @@ core_tick(struct core *core, uint64_t now)
 {
 	if (now > core->now)
 		core->now = now;
+	core->log_reads = 0;
 	if (core->role != CORE_LEADER) {
 		if (core->now >= core->deadline)
 			vote_on_deadline(core);

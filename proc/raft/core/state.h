@@ -19,6 +19,7 @@
 #define INFLIGHT_MAX 32 /* unanswered appends to a peer */
 #define INFLIGHT_BYTES_MAX (8 * MIB)
 #define OUT_BYTES_MAX (8 * MIB) /* of entries' data handed out at a time */
+#define LOG_READS_MAX 2 /* appends a tick that are read from the log to follow unanswered ones */
 #define ROUNDS_KEPT 64
 #define WINDOW_RESERVE 16 /* slots that only no-ops and configurations may take */
 #define PEERS_MAX (PEER_MEMBERS_MAX + 1) /* one may be leaving */
@@ -73,6 +74,7 @@ struct core {
 	struct core_config config;
 	uint64_t now;
 	uint64_t random;
+	uint32_t log_reads; /* wanted since the last tick, see LOG_READS_MAX */
 
 	uint64_t term, vote;
 	enum core_role role;
