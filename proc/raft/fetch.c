@@ -31,6 +31,7 @@ fetch(struct raft *raft)
 	if (taking->next > taking->unwritten)
 		message.round = taking->next - taking->unwritten;
 	link_send(raft, &message);
+	raft->proc.more = true; /* it is flushed in a turn */
 }
 
 static void

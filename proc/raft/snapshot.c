@@ -79,6 +79,7 @@ snapshot_wanted(struct raft *raft, uint64_t peer)
 	giving->peer = peer;
 	giving->since = raft_now_ns();
 	raft->wanted = raft->fed;
+	raft->proc.more = true;
 	log_as("snapshot", "sending the database to the node at %s, for its log can't be filled",
 	    link->address);
 }
