@@ -11,17 +11,21 @@
 #include "proto/ipc_fields_node.h"
 
 #define PATIENCE_MS 10000 /* with a silent connection: the next one goes on where it ended */
-#define READ_SIZE ((SIPHASH_LANES + 1) * SNAPSHOT_PART)
+/* As many frames as are proven together, and so little of the next that moving it costs nothing. */
+#define HELD_MAX (SIPHASH_LANES * (SNAPSHOT_PART + KIB))
 
-/* Waits for more of a frame. */
+/* Waits for more of a frame.  One that is longer than all there is room for is no part. */
 static bool
 read_more(struct parts *parts)
 {
 	struct pollfd pfd = { parts->stream, POLLIN, 0 };
-	uint8_t *room = buf_reserve(&parts->in, READ_SIZE);
+	size_t size = HELD_MAX - buf_size(&parts->in);
+	uint8_t *room;
 	ssize_t n;
 
-	while ((n = read(parts->stream, room, READ_SIZE)) == -1)
+	buf_compact(&parts->in);
+	room = buf_reserve(&parts->in, size);
+	while ((n = read(parts->stream, room, size)) == -1)
 		if ((errno != EAGAIN && errno != EINTR) || poll(&pfd, 1, PATIENCE_MS) == 0)
 			return (false);
 	buf_advance(&parts->in, (size_t)n);
@@ -49,7 +53,6 @@ parts_next(struct parts *parts, struct peer_message *message)
 
 	buf_take(&parts->in, parts->taken);
 	parts->taken = 0;
-	buf_tidy(&parts->in);
 	while ((size = seal_frame_size(&parts->seal, &parts->in)) == 0)
 		if (!read_more(parts))
 			return (false);
