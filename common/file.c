@@ -201,14 +201,23 @@ real_list(struct file_dir *dir, void (*each)(void *, const char *), void *arg)
 	return (error == 0 ? 0 : -1);
 }
 
-static int64_t
-real_free_space(struct file_dir *dir)
+int64_t
+file_free_space(int fd)
 {
 	struct statvfs vfs;
 
-	if (fstatvfs(fd_of(dir), &vfs) == -1)
+	if (fstatvfs(fd, &vfs) == -1)
 		return (-1);
+	/* One without a limit tells no size: ramfs, a tmpfs of size 0. */
+	if (vfs.f_blocks == 0)
+		return (INT64_MAX / 2);
 	return ((int64_t)vfs.f_bavail * (int64_t)vfs.f_frsize);
+}
+
+static int64_t
+real_free_space(struct file_dir *dir)
+{
+	return (file_free_space(fd_of(dir)));
 }
 
 static const struct file_ops real_ops = {

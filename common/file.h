@@ -57,6 +57,8 @@ struct file_dir {
 	const struct file_ops *ops;
 };
 
+/* Bytes that can be written to the file system of this file; -1 with errno. */
+int64_t file_free_space(int fd);
 /* Closes all descriptors from this one on. */
 void file_close_from(int lowest);
 

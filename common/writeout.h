@@ -1,10 +1,11 @@
 /*
- * A large file that is written from its beginning to its end, beside others that flush: the disk gets it in
- * pieces, each when the last one is there, for a flush waits for what is on its way.  Others' space stays free.
+ * A large file that is written from its beginning to its end, beside others that flush.  Their flushes wait for
+ * all that is in the disk's cache, so this one is flushed as it grows.  Others' space stays free.
  */
 #ifndef COMMON_WRITEOUT_H
 #define COMMON_WRITEOUT_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -15,7 +16,9 @@ struct writeout {
 	uint64_t done; /* and so many the disk was given */
 };
 
-/* 0; -1 with errno, which is ENOSPC where too little would stay free. */
+/* Whether its disk would take so much more, as far as is known. */
+bool writeout_has_room(const struct writeout *, uint64_t len);
+/* 0; -1 with errno, which is ENOSPC where too little would stay free: the file is of no use then. */
 int writeout_add(struct writeout *, const void *data, size_t len);
 
 #endif

@@ -7,7 +7,6 @@
 
 #include <sqlite3.h>
 #include <stdint.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -17,6 +16,7 @@
 int LLVMFuzzerTestOneInput(const uint8_t *, size_t);
 
 #define SCRIPT_PAGE 4096
+#define MODE_AT 18
 
 static uint64_t
 size_of(int file)
@@ -31,11 +31,17 @@ size_of(int file)
 static void
 open_database(int file)
 {
-	char name[64];
+	sqlite3_int64 size = (sqlite3_int64)size_of(file);
+	uint8_t *bytes = sqlite3_malloc64((sqlite3_uint64)size);
 	sqlite3 *db;
 
-	(void)snprintf(name, sizeof(name), "file:/proc/self/fd/%d?immutable=1", file);
-	if (sqlite3_open_v2(name, &db, SQLITE_OPEN_READONLY | SQLITE_OPEN_URI, NULL) != SQLITE_OK ||
+	if (pread(file, bytes, (size_t)size, 0) != size || bytes[MODE_AT] != 2 ||
+	    bytes[MODE_AT + 1] != 2)
+		abort();
+	bytes[MODE_AT] = bytes[MODE_AT + 1] = 1; /* in memory there is no WAL */
+	if (sqlite3_open(":memory:", &db) != SQLITE_OK ||
+	    sqlite3_deserialize(db, "main", bytes, size, size, SQLITE_DESERIALIZE_FREEONCLOSE) !=
+		SQLITE_OK ||
 	    sqlite3_exec(db, "SELECT count(*) FROM sqlite_schema", NULL, NULL, NULL) != SQLITE_OK)
 		abort();
 	(void)sqlite3_close(db);

@@ -9,6 +9,7 @@
 #include <stddef.h>
 
 #include <cmocka.h>
+#include <sqlite3.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -63,6 +64,26 @@ test_no_database(void **state)
 	assert_int_equal(take(head, sizeof(head), 0), CHECKER_BAD);
 }
 
+/* Files in memory, as here and in fuzzing, are on a file system that tells no size. */
+static void
+test_a_database(void **state)
+{
+	sqlite3_int64 size;
+	uint8_t *bytes;
+	sqlite3 *db;
+
+	assert_int_equal(sqlite3_open(":memory:", &db), SQLITE_OK);
+	assert_int_equal(
+	    sqlite3_exec(db, "CREATE TABLE t AS SELECT 1", NULL, NULL, NULL), SQLITE_OK);
+	bytes = sqlite3_serialize(db, "main", &size, 0);
+	bytes[18] = bytes[19] = 2; /* with a WAL */
+	assert_int_equal(take(bytes, (uint32_t)size, 0), CHECKER_GOOD);
+	bytes[size / 2] = 99; /* the kind of the table's page */
+	assert_int_equal(take(bytes, (uint32_t)size, 0), CHECKER_BAD);
+	sqlite3_free(bytes);
+	(void)sqlite3_close(db);
+}
+
 static void
 test_no_earlier_parts(void **state)
 {
@@ -74,6 +95,7 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_no_database),
+		cmocka_unit_test(test_a_database),
 		cmocka_unit_test(test_no_earlier_parts),
 	};
 

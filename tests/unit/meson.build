@@ -90,6 +90,7 @@ unit_tests = {
         '../../proc/http/conn/tls_log.c'), [ssl_dep, crypto_dep]],
     'tls_memory': [files('../../proc/http/conn/tls_memory.c'), [crypto_dep]],
     'utf8': [[], []],
+    'writeout': [[], []],
 }
 
 foreach name, parts : unit_tests

@@ -8,10 +8,8 @@
 
 #include <sys/mman.h>
 #include <sys/prctl.h>
-#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
-#include <sys/statvfs.h>
 
 #include <errno.h>
 #include <fcntl.h>
@@ -38,7 +36,6 @@
 #include "proc/sql/store/pagesums.h"
 
 #define PIECE (128 * KIB) /* a multiple of every page's size; the socket takes the next meanwhile */
-#define NICE 6 /* who waits for a write comes first */
 #define STEPS_PER_LOOK 100000 /* opcodes between two looks whether the client is still there */
 #define HEAD_SIZE 100 /* of a database's file, all its fields are there */
 #define MODE_AT 18 /* two bytes of it: 1 for a journal, 2 for a WAL */
@@ -306,15 +303,13 @@ check_script(struct intake *in, const uint8_t *bytes)
 	const char *text = (const char *)bytes;
 	size_t len = in->out.size, at, n;
 	struct error error;
-	struct statvfs disk;
 	uint32_t page = 0;
 
 	if (in->out.size > SCRIPT_MAX)
 		return (judge(in, CHECKER_BAD, "the script is longer than 4 GB: send it in parts"));
 	if (utf8_open(&text, &len, true, &error) == -1)
 		return (judge(in, CHECKER_BAD, error.text));
-	if (fstatvfs(in->out.file, &disk) == 0 &&
-	    (uint64_t)disk.f_bavail * disk.f_frsize < in->out.spare + 2 * in->out.size)
+	if (!writeout_has_room(&in->out, 2 * in->out.size))
 		return (fail(in, ENOSPC));
 	for (at = 0; at < in->out.size; at += n) {
 		n = in->out.size - at < SCRIPT_PAGE ? in->out.size - at : SCRIPT_PAGE;
@@ -436,7 +431,6 @@ live(int fd, struct sandbox_place place, pid_t parent, void *page)
 	place.master = parent;
 	place.directory = NULL;
 	(void)prctl(PR_SET_NAME, "rqlited-check");
-	(void)setpriority(PRIO_PROCESS, 0, NICE);
 	sandbox_enter(&check_sandbox, &place, report, sizeof(report));
 	serve(STDERR_FILENO + 1);
 }

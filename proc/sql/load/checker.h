@@ -2,8 +2,7 @@
  * The checker: a process that sql forks before it has anything to lose.  It takes in a
  * database that a client sends, or another node, and judges it.  Who made that file may have
  * made it to break SQLite, so the checker has no right but to what it is handed: the
- * stream it comes on, the file it goes to, and one for the sums of its pages.  It gives way to all
- * others who want a processor.
+ * stream it comes on, the file it goes to, and one for the sums of its pages.
  *
  * On the stream comes the database, and then its size in 8 bytes: so what broke off is not
  * taken for whole.  The file is flushed when it is called good, and is in WAL mode.
