@@ -180,7 +180,7 @@ def copy(source, target):
 def votes(node):
     """It starts anew with the database."""
     with contextlib.suppress(OSError, http.client.HTTPException, KeyError, ValueError):
-        return status(node)["store"]["raft"]["voter"]
+        return node.get("/readyz").status == 200 and status(node)["store"]["raft"]["voter"]
     return False
 
 
@@ -201,9 +201,10 @@ def join_one(big):
             marks.append(time.perf_counter())
             ceiling = copy(big, big.with_name("copy"))
             marks.append(time.perf_counter())
-            node = cluster.add()
+            node = cluster.launch()
             while not votes(node):
-                time.sleep(0.05)  # to ask costs it time
+                assert time.perf_counter() < marks[-1] + 600 and node.process.poll() is None, node.log
+                time.sleep(0.05)  # to ask costs it time, and the clients too: they are in this process
             marks.append(time.perf_counter())
         assert clients.failed == []
         return [clients.p99(*pair) for pair in zip(marks, marks[1:])] + [ceiling, marks[3] - marks[2]]
