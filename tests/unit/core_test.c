@@ -315,34 +315,6 @@ a_peer_without_answers_is_sent_no_more(void **state)
 	end_world();
 }
 
-/* Clients wait while the leader reads its log. */
-static void
-who_is_far_behind_gets_little_at_a_time(void **state)
-{
-	uint32_t i;
-
-	world_init(&world, NULL);
-	world.config.window = 2 * PEER_ENTRIES_MAX; /* it takes whole messages */
-	world_found(&world, 3);
-	elect(1);
-	world_crash(&world, 3);
-	for (i = 0; i < 20 * PEER_ENTRIES_MAX; i++) {
-		assert_int_equal(world_propose(&world, 1, "x"), CORE_OK);
-		world_settle(&world, 1);
-		world_quiesce(&world);
-	}
-	world_start(&world, 3);
-	for (i = 0; i < 300; i++) {
-		uint64_t before = world.nodes[3].last;
-
-		world_pass(&world, 1);
-		/* Three messages from the log, and what is in the window. */
-		assert_in_range(world.nodes[3].last - before, 0, (3 + 2) * PEER_ENTRIES_MAX);
-	}
-	assert_int_equal(world.nodes[3].last, world.nodes[1].last);
-	end_world();
-}
-
 static void
 a_sick_node_is_found(void **state)
 {
@@ -712,7 +684,6 @@ main(void)
 		cmocka_unit_test(reads_are_bounded),
 		cmocka_unit_test(reads_outlive_the_last_peer),
 		cmocka_unit_test(a_peer_without_answers_is_sent_no_more),
-		cmocka_unit_test(who_is_far_behind_gets_little_at_a_time),
 		cmocka_unit_test(a_sick_node_is_found),
 		cmocka_unit_test(large_entries_are_waited_for),
 		cmocka_unit_test(a_quiet_cluster_only_beats),

@@ -25,6 +25,7 @@ unit_tests = {
     'basic': [[], [http_parts_dep]],
     'bind': [[], [exec_dep]],
     'buf': [[], []],
+    'catchup': [files('../scenario/world.c'), [core_dep]],
     'chan': [[], []],
     'block': [handshake_files + files('../../common/shadowkey.c', '../../common/shadowmethods.c'),
         [ssl_dep, crypto_dep, tls_dep]],
