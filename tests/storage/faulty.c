@@ -7,7 +7,8 @@
  * happened is said on standard error.
  *
  * "load N 0" does not fail: the process stands still before the n-th flush or change of a
- * name since it began to receive a database, so that it can be killed there.
+ * name since it began to receive a database, so that it can be killed there.  "step N 0" counts
+ * them from its start.  ARGV0.next, if it is there, becomes the plan of the next process.
  */
 #include <sys/syscall.h>
 #include <sys/uio.h>
@@ -32,6 +33,7 @@ enum fault {
 	FAULT_OPEN,
 	FAULT_NAME, /* a rename, an unlink */
 	FAULT_LOAD,
+	FAULT_STEP,
 };
 
 static enum fault planned;
@@ -47,8 +49,8 @@ __attribute__((constructor)) static void
 read_plan(int argc, char **argv)
 {
 	static const char *const kinds[] = { "none", "write", "short", "sync", "malloc", "read",
-		"open", "name", "load" };
-	char path[4096], text[64], kind[16];
+		"open", "name", "load", "step" };
+	char path[4096], next[4096], text[64], kind[16];
 	ssize_t n;
 	int fd;
 
@@ -62,6 +64,8 @@ read_plan(int argc, char **argv)
 	if (unlink(path) == -1 ||
 	    sscanf(text, "%15s %ld %d", kind, &calls_left, &planned_errno) != 3)
 		abort();
+	(void)snprintf(next, sizeof(next), "%s.next", argv[0]);
+	(void)rename(next, path);
 	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++)
 		if (strcmp(kind, kinds[i]) == 0)
 			planned = (enum fault)i;
@@ -72,9 +76,9 @@ static bool
 strikes(enum fault kind)
 {
 	static const char words[] = "[fault] it fails now\n";
+	bool counts = planned == FAULT_STEP || (planned == FAULT_LOAD && receives);
 
-	if (planned == FAULT_LOAD && receives && (kind == FAULT_SYNC || kind == FAULT_NAME) &&
-	    --calls_left == 0) {
+	if (counts && (kind == FAULT_SYNC || kind == FAULT_NAME) && --calls_left == 0) {
 		(void)!write(STDERR_FILENO, words, sizeof(words) - 1);
 		for (;;)
 			(void)poll(NULL, 0, -1);
