@@ -188,9 +188,11 @@ static void
 stall(struct sim *sim, struct node *node, int code)
 {
 	struct executor *executor = &node->machine.executor;
+	/* The store sees that before a write fails. */
+	bool full = code == SQLITE_FULL && node->faults.capacity == 0;
 
 	if ((code & 0xff) == SQLITE_CORRUPT || (code & 0xff) == SQLITE_NOTADB ||
-	    node->faults.failed_writes == 0)
+	    (node->faults.failed_writes == 0 && !full))
 		sim_fail(sim, "n%u: its database fails at %llu: %s", node->slot,
 		    (unsigned long long)node->machine.state.index + 1, sqlite3_errstr(code));
 	TRACE(sim, "n%u can not apply: %s", node->slot, sqlite3_errstr(code));
