@@ -30,6 +30,15 @@ is_member(struct raft *raft)
 		NULL);
 }
 
+bool
+join_is_pending(struct raft *raft)
+{
+	const struct peer_member *self =
+	    peer_configuration_find(core_members(raft->core), identity_id(&raft->identity));
+
+	return (self != NULL ? self->suffrage == PEER_JOINING : raft->join.active);
+}
+
 void
 join_start(struct raft *raft)
 {

@@ -44,6 +44,8 @@ struct newcomer {
 
 /* The node's log is open: joins, if it is to. */
 void join_start(struct raft *);
+/* Whether this node is on its way in, and not yet what it asked to be. */
+bool join_is_pending(struct raft *);
 /* Goes over the list once, for bootstrap.c. */
 void join_round(struct raft *);
 /* Goes on with what is due; returns when there is more to do. */

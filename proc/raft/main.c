@@ -156,7 +156,10 @@ on_file(void *state, enum ipc_file kind, enum role role, unsigned number, int fd
 	close(fd);
 }
 
-/* Who leads, as the core knows him: by the members' names; us by the name we go by now. */
+/*
+ * Who leads, as the core knows him: by the members' names; us by the name we go by now.  A newcomer
+ * names nobody, and so is not ready, before it has its vote: operators count on it from then on.
+ */
 static void
 publish_leader(struct raft *raft, const struct core_status *status, bool ready)
 {
@@ -169,7 +172,7 @@ publish_leader(struct raft *raft, const struct core_status *status, bool ready)
 		name = raft->settings.node_id;
 		address = raft->settings.raft_adv_addr;
 		api = raft->settings.api;
-	} else if (status->role != CORE_LEADER && status->leader != 0) {
+	} else if (status->role != CORE_LEADER && status->leader != 0 && !join_is_pending(raft)) {
 		leader = peer_configuration_find(core_members(raft->core), status->leader);
 	}
 	if (leader != NULL) {

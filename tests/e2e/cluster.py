@@ -31,7 +31,7 @@ class Cluster:
 
     def add(self, *flags, **more):
         """One more member."""
-        return settled(self.launch(*flags, **more).wait_ready())
+        return self.launch(*flags, **more).wait_ready()
 
     def add_behind(self, wires, prepare=lambda node: None):
         """One more, whom the others reach by way of these only."""
@@ -42,7 +42,7 @@ class Cluster:
         if self.nodes:
             node.flags += ["-join", "127.0.0.1:%d" % getattr(self.nodes[0], "advertised", self.nodes[0].raft_port)]
         self.nodes.append(node)
-        return settled(node.start())
+        return node.start()
 
     def close(self):
         for node in self.nodes:
@@ -142,24 +142,6 @@ class Clients:
 
 def status(node):
     return node.get("/status").json
-
-
-def settled(node):
-    """A newcomer is ready a moment before it has its vote: what a test does to members must not fall in between."""
-    def raft():
-        with contextlib.suppress(OSError, http.client.HTTPException, KeyError, ValueError):
-            return status(node)["store"]["raft"]
-        return {}
-
-    def votes():
-        seen.update(raft())
-        return seen.get("voter")
-
-    seen = raft()  # nothing, where it takes a password
-    if seen and not any(flag.startswith("-raft-non-voter") for flag in node.flags):
-        wait_for(votes, LIMIT, "a vote")
-        wait_for(lambda: raft().get("commit_index", 0) >= seen["last_log_index"], LIMIT, "the commit of the vote")
-    return node
 
 
 def state(node):

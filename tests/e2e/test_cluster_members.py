@@ -1,5 +1,6 @@
 """Members leave, and come again."""
 
+import contextlib
 import json
 import shutil
 import time
@@ -7,6 +8,7 @@ import time
 import pytest
 from cluster import Cluster, move, state, status, write
 from conftest import Node, wait_for
+from wires import Wires
 
 
 REMOVED = "this node was removed from the cluster: to have it back, start it with -join"
@@ -59,6 +61,15 @@ def counted(node):
     found = node.get("/debug/vars").json
     return [found["cluster"]["num_join_req"],
             *[found["store"][name] for name in ("num_joins", "num_ignored_joins", "num_removed_before_joins")]]
+
+
+def test_who_is_ready_has_his_vote():
+    """Operators stop the next node then, and /nodes lists only voters."""
+    with contextlib.closing(Wires()) as wires, contextlib.closing(Cluster(1)) as cluster:
+        wires.pause = 0.1
+        cluster.add_behind(wires)
+        for node in cluster.nodes:
+            assert sorted(node.get("/nodes").json) == ["1", "2"]
 
 
 def test_joins_are_counted(cluster):
