@@ -249,7 +249,8 @@ take_parts(struct intake *in, const struct checker_ask *ask)
 		in->verdict->parts = parts.next;
 	}
 	if (result == 0) {
-		memcpy(in->verdict->at, part.entries[1].data, part.entries[1].len);
+		if (part.entries[1].len > 0)
+			memcpy(in->verdict->at, part.entries[1].data, part.entries[1].len);
 		in->verdict->at_len = part.entries[1].len;
 		parts_end(&parts);
 		in->stream = -1;
